@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.balsa.client.Auth;
 import dev.balsa.client.BalsaClient;
+import dev.balsa.client.Delete;
 import dev.balsa.client.KeyRange;
 import dev.balsa.client.NotAllowedException;
 import dev.balsa.client.Put;
@@ -103,6 +104,42 @@ class EmbeddedQueueTest {
       assertEquals("sent", client.kv().get("receipt").await().orElseThrow().valueText());
       QueueStatus status = queue.status();
       assertEquals(List.of(0L, 1L), List.of(status.backlog(), status.deadLetters()));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void resultsThatAreLargerThanTheirTasksLeaveRoomForLocks() {
+    try (EmbeddedBalsa balsa =
+        EmbeddedBalsa.builder()
+            .flag("quota-backend-bytes", "4000000")
+            .flag("auto-compaction-retention", "0")
+            .start()) {
+      BalsaClient client = balsa.client();
+      WorkQueue<String> queue = WorkQueue.of(client, "q", String.class);
+      for (int i = 0; i < 1_000; i++) {
+        queue.add("small").await();
+      }
+      Worker worker =
+          queue.work(
+              1,
+              task -> {
+                Txn result = Txn.of(Put.of("receipts/" + task.uid(), "x".repeat(8_000)));
+                Txn finishing = result.then(Delete.key("q/#queue/state/running/none"));
+                try {
+                  client.kv().commit(finishing).await();
+                } catch (RetryLaterException full) {
+                  ran.add("refused");
+                  task.finish(result);
+                }
+              });
+      Eventually.until("a result is refused", () -> !ran.isEmpty());
+      for (int i = 0; i < 100; i++) {
+        client.locks().acquire("lock-" + i, HOUR).await();
+      }
+      worker.close(Duration.ZERO);
+      assertEquals(
+          List.of(0L, 0L), List.of(queue.status().deadLetters(), queue.status().delayed()));
     }
   }
 

@@ -33,7 +33,7 @@ final class HandlerPool {
 
   // Guarded by this. A pool thread needs no memory for them, so a full heap cannot end it.
   private final Queue<CallbackThread> waiting = new ArrayDeque<>();
-  private final ArrayList<PoolThread> idle = new ArrayList<>();
+  private final ArrayList<PoolThread> idle = new ArrayList<>(1);
   private PoolThread woken;
   private boolean hasNews;
 

@@ -58,8 +58,8 @@ public interface TaskRun<V> {
    * finished yet. Then try again, or pass {@code Txn.of()} to finish it without a result. If the
    * handler just returns, its attempt has failed.
    *
-   * <p>A full embedded store admits the transaction if no value exceeds 8 KiB. Otherwise this waits
-   * for room.
+   * <p>A full embedded store admits the transaction if no value exceeds 8 KiB, while its reserve
+   * lasts. Otherwise this waits for room.
    *
    * <p>To add a task with the ID of this one, use {@link #finish(Stm.Tx)}.
    *
@@ -70,7 +70,8 @@ public interface TaskRun<V> {
   /**
    * Finishes the task when an {@link Stm} of the queue's client commits. If this attempt no longer
    * holds the task by then, the {@code Stm} throws {@link Stm.ConditionFailedException}. The ID of
-   * the task is free for the rest of the function.
+   * the task is free for the rest of the function. Unlike {@link #finish(Txn)}, it does not wait
+   * for room: if a full store refuses the result, the attempt fails.
    */
   void finish(Stm.Tx tx);
 

@@ -109,7 +109,9 @@ final class TaskState {
 
   private static IllegalStateException damaged(Bytes key) {
     return new IllegalStateException(
-        "the key " + key + " is not the state of a task; delete it, or restore its value");
+        "the key "
+            + key
+            + " is not the state of a task; restore its value, or delete it if no queue has written it");
   }
 
   private Optional<String> text(String field) {

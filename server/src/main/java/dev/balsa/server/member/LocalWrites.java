@@ -80,6 +80,10 @@ final class LocalWrites implements WriteApi {
         && CoordinationWrites.isSmall(kind, body, store.view())
         && quota.reserveForCoordination(costBytes)) {
       return null;
+    } else if (quota.keepsReserve()
+        && CoordinationWrites.finishesTask(kind, body)
+        && quota.reserveForResult(costBytes)) {
+      return null;
     } else if (makesRoom.test(costBytes)) {
       return EtcdError.REQUEST_TOO_MANY_REQUESTS;
     } else if (!alarmed && freeingSpace.getAsBoolean()) {

@@ -160,11 +160,20 @@ public final class QuotaGuard {
 
   /** Like {@link #reserve}, for a write that may use the reserve. */
   boolean reserveForCoordination(long costBytes) {
+    return reserveBeyond(costBytes, QUOTA_PER_EXCESS);
+  }
+
+  /** The result of a task may take more than its task frees, so it leaves half to the others. */
+  boolean reserveForResult(long costBytes) {
+    return reserveBeyond(costBytes, 2 * QUOTA_PER_EXCESS);
+  }
+
+  private boolean reserveBeyond(long costBytes, int quotaPerExcess) {
     if (fullAtBytes == 0) {
       fullAtBytes = sizeBytes.get();
     }
     long base = Math.max(quotaBytes, fullAtBytes);
-    return reserve(costBytes, base + Math.min(base / QUOTA_PER_EXCESS, Long.MAX_VALUE - base));
+    return reserve(costBytes, base + Math.min(base / quotaPerExcess, Long.MAX_VALUE - base));
   }
 
   private boolean reserve(long costBytes, long limitBytes) {

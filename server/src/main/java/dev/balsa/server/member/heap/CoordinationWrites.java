@@ -31,23 +31,25 @@ public final class CoordinationWrites {
 
   private CoordinationWrites() {}
 
-  /**
-   * Whether a request grants a lease, all its puts coordinate and have small values, or it finishes
-   * a task.
-   */
+  /** Whether a request grants a lease, or all its puts coordinate and have small values. */
   public static boolean isSmall(CommandKind kind, byte[] body, View view) {
+    return kind == CommandKind.LEASE_GRANT
+        || putsOnly(decode(kind, body), put -> includes(put, view));
+  }
+
+  /** Whether a request removes a running task, and stores only small results. */
+  public static boolean finishesTask(CommandKind kind, byte[] body) {
+    return kind == CommandKind.TXN && finishesTask(decode(kind, body));
+  }
+
+  private static Op decode(CommandKind kind, byte[] body) {
     try {
-      if (kind == CommandKind.LEASE_GRANT) {
-        return true;
-      }
-      Op op = HeapCost.decode(kind, body);
-      return putsOnly(op, put -> includes(put, view)) || finishesTask(op);
+      return HeapCost.decode(kind, body);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("not a request of this kind: " + kind, e);
     }
   }
 
-  /** Whether an operation removes a running task, which frees room, and stores a small result. */
   static boolean finishesTask(Op op) {
     return deletesRunningTask(op) && putsOnly(op, _ -> true);
   }

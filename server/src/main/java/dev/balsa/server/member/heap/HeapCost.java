@@ -33,6 +33,8 @@ record HeapCost(
   /** The kinds of writes, in the order in which a filling member refuses them. */
   enum Priority {
     ORDINARY(28),
+    /** The result of a task, which may take more room than its task frees. */
+    RESULT(29),
     LOCK(30),
     /** Tombstones may have taken a full member beyond its share. */
     COMPACTOR(40);
@@ -93,7 +95,7 @@ record HeapCost(
           HeapCost puts = ofPuts(op, view);
           boolean finishes =
               puts.priority == Priority.ORDINARY && CoordinationWrites.finishesTask(op);
-          yield (finishes ? puts.as(Priority.LOCK) : puts)
+          yield (finishes ? puts.as(Priority.RESULT) : puts)
               .deleting(kept + deletionBytes(op, view, maxDeletionBytes), keeps);
         }
         case LEASE_GRANT -> {

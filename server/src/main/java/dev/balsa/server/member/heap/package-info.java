@@ -12,6 +12,7 @@
  *   <li>At 85 %, or if a write does not fit, the leader compacts the older half of the history, as
  *       long as that makes room and no voter keeps its history.
  *   <li>At 87.5 %, puts and grants are refused.
+ *   <li>At 90.6 %, so are the small results with which the handlers of a queue finish their tasks.
  *   <li>At 93.75 %, so are leases of up to ten minutes, and the {@link
  *       dev.balsa.server.member.heap.CoordinationWrites} of locks, elections, jobs and partitions.
  *       The writes that a lock guards are ordinary ones.

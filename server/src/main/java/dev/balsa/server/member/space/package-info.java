@@ -30,8 +30,8 @@
  * mode. Without a directory and a quota of your own, only a retention turns that off. An embedded
  * member raises no {@code NOSPACE} in the log: it refuses the application's writes at 95 % of its
  * quota, and admits {@link dev.balsa.server.member.heap.CoordinationWrites} with values of up to 8
- * KiB until 125 % of the quota, or of a store that was larger already. While it is full, the
- * history is compacted whenever it takes a twentieth of the quota, or a thirty-second of the heap
- * share.
+ * KiB until 125 % of the quota, or of a store that was larger already. The results that finish
+ * tasks get half of that excess. While it is full, the history is compacted whenever it takes a
+ * twentieth of the quota, or a thirty-second of the heap share.
  */
 package dev.balsa.server.member.space;

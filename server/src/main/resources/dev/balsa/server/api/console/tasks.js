@@ -55,7 +55,7 @@ export async function workQueue(name, letters, options) {
     { ...below('due/later/'), count_only: true },
     { ...below('due/later/'), range_end: encode(prefixEnd(stateKey(name, 'due/later/' + time(now)))), limit: 1 },
     { ...below('due/ready/'), limit: 1 },
-    { ...below('running/'), count_only: true },
+    { ...below('running/'), limit: 1 },
     { ...below('dead/'), limit: letters },
     below('workers/'),
   ].map(range => read({ ...range, revision: values.header.revision })));
@@ -65,7 +65,7 @@ export async function workQueue(name, letters, options) {
   const delayed = later.count - due.count;
   // Only a worker takes back the tasks of one that has died.
   const running = workers.count && held.count;
-  const [oldest] = [...due.kvs, ...ready.kvs].map(stateOf).sort((a, b) => Number(a.due) - Number(b.due));
+  const [oldest] = [...due.kvs, ...ready.kvs, ...(workers.count ? [] : held.kvs)].map(stateOf).sort((a, b) => Number(a.due) - Number(b.due));
   return {
     name, delayed, running,
     backlog: Math.max(0, all.count - delayed - running - dead.count),
