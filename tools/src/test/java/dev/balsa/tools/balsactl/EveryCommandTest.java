@@ -64,6 +64,11 @@ class EveryCommandTest {
       job delete none !> there is no job
       group list => PARTITIONS
       group status none !> no live instance
+      queue list => BACKLOG
+      queue status none !> no queue
+      queue dead-letters none !> no queue
+      queue retry none uid !> none
+      queue delete none uid !> none
       cluster status => Voters:
       cluster set-voters 1 => is set to 1
       cluster pause => paused
