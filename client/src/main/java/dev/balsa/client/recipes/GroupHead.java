@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  * <p>A mirror, or a restore that lowers the revision, can leave stamps of another history. While
  * one is ahead of the store, the search reads the whole group.
  *
- * <p>Its pages need not be of one revision. An older task would be in any of them, and whoever
- * removes the task that it finds leaves a marker for the next.
+ * <p>Its pages need not be of one revision. An older task would be in any of them, and the
+ * transaction that removes the task that it finds leaves a marker for the next.
  */
 final class GroupHead {
 

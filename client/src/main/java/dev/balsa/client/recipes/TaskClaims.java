@@ -37,7 +37,7 @@ final class TaskClaims {
   private final LongSupplier nowMillis;
   private final Winner winner;
 
-  /** A claim that arrived after the worker's key had gone would be taken back by nobody. */
+  /** A claim that arrived after the worker's key had gone would never be taken back. */
   private final Compare alive;
 
   /** The tasks that this session may hold: from its claim until the store has their outcome. */
