@@ -555,8 +555,10 @@
             </statelessTestsetInfoReporter>
             <trimStackTrace>false</trimStackTrace>
             <properties>
+              <!-- On its own thread, a test also times out in a wait that ignores interrupts, and the failure shows where it waited. -->
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 10 m
+                junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               </configurationParameters>
             </properties>
           </configuration>

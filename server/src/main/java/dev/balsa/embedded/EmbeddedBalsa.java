@@ -561,7 +561,8 @@ public final class EmbeddedBalsa implements AutoCloseable {
      * waits for others. Requests wait for the member until their timeout. Invalid settings are
      * thrown as by {@link #start}; for all other outcomes, see {@link EmbeddedBalsa#ready}. The
      * caller closes the result in any case. Instances that start together on one host each need a
-     * {@link #port}: only {@link #start} tries another if the one that it chose has been taken.
+     * {@link #port} and a {@link #clientPort}: only {@link #start} tries other ports if one that it
+     * chose has been taken.
      */
     public EmbeddedBalsa startAsync() {
       EmbeddedBalsa balsa = new EmbeddedBalsa(draft.assemble());

@@ -118,6 +118,7 @@ class DebugLoggingTest {
     return EmbeddedBalsa.builder()
         .join("127.0.0.1:" + ports[0], "127.0.0.1:" + ports[1])
         .port(ports[index])
+        .clientPort(Ports.free())
         .voters(ports.length)
         .joinSecret(directory.resolve("secret"))
         .startTimeout(Duration.ofMinutes(1))

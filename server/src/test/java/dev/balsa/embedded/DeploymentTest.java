@@ -45,6 +45,7 @@ class DeploymentTest {
     return EmbeddedBalsa.builder()
         .join(Arrays.stream(ports).mapToObj(port -> "127.0.0.1:" + port).toArray(String[]::new))
         .port(ports[index])
+        .clientPort(Ports.free())
         .log(new Said());
   }
 

@@ -113,6 +113,7 @@ class FullHistoryTest {
       for (int i = 0; i < 3; i++) {
         instances.add(
             instance(i, 3)
+                .clientPort(Ports.free())
                 .encryptionKey(key)
                 .joinSecret(secret)
                 .flag("root-password", "secret")

@@ -245,7 +245,12 @@ class FullStoreTest {
     List<EmbeddedBalsa> instances = new ArrayList<>();
     try (var writers = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int port : ports) {
-        instances.add(limited("app-" + port, 64 << 20).join(join).port(port).startAsync());
+        instances.add(
+            limited("app-" + port, 64 << 20)
+                .join(join)
+                .port(port)
+                .clientPort(Ports.free())
+                .startAsync());
       }
       instances.forEach(each -> each.ready().join());
       List<? extends Future<?>> filling =

@@ -53,6 +53,7 @@ class GrowAndShrinkTest {
         .name(name)
         .join(list)
         .port(ports[slot])
+        .clientPort(Ports.free())
         .joinSecretValue(SECRET)
         .flag("election-timeout", "500");
   }

@@ -23,6 +23,8 @@ import dev.balsa.server.config.AutoCompaction;
 import dev.balsa.server.config.BalsaConfig;
 import dev.balsa.server.config.HttpSettings;
 import dev.balsa.server.platform.tls.TestAuthority;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,7 @@ class JoinedMembersTest {
   private final String addresses =
       Arrays.stream(ports).mapToObj(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
   private final List<EmbeddedBalsa> instances = new ArrayList<>();
+  private final Said log = new Said();
 
   @AfterEach
   void closeAll() {
@@ -59,7 +62,7 @@ class JoinedMembersTest {
   }
 
   private EmbeddedBalsa.Builder joining() {
-    return EmbeddedBalsa.builder().join(addresses).log(new Said());
+    return EmbeddedBalsa.builder().join(addresses).log(log);
   }
 
   private EmbeddedBalsa.Builder instance(int index) {
@@ -67,7 +70,10 @@ class JoinedMembersTest {
   }
 
   private EmbeddedBalsa.Builder withDirectory(int index) {
-    return joining().port(ports[index]).directory(directory.resolve("app-" + index));
+    return joining()
+        .port(ports[index])
+        .clientPort(Ports.free())
+        .directory(directory.resolve("app-" + index));
   }
 
   private EmbeddedBalsa started(EmbeddedBalsa.Builder builder) {
@@ -80,7 +86,16 @@ class JoinedMembersTest {
     for (int i = 0; i < 3; i++) {
       started(settings.apply(withDirectory(i)));
     }
-    instances.forEach(each -> each.ready().join());
+    awaitStarts();
+  }
+
+  /** Ends as soon as one start fails, because the others would wait for that member for ever. */
+  private void awaitStarts() {
+    Eventually.value(
+        "all instances are ready",
+        Duration.ofMinutes(2),
+        log::toString,
+        _ -> !instances.stream().map(each -> each.ready().getNow(null)).toList().contains(null));
   }
 
   private static long put(BalsaClient client, String key, String value) {
@@ -255,7 +270,7 @@ class JoinedMembersTest {
     }
     EmbeddedBalsa last =
         started(joining().name("last").temporaryDirectory(directory.resolve("last")));
-    instances.forEach(each -> each.ready().join());
+    awaitStarts();
     put(last.client(), "a", "1");
     instances.get(0).close();
     Thread.currentThread().interrupt(); // as after shutdownNow()
@@ -350,6 +365,17 @@ class JoinedMembersTest {
   }
 
   @Test
+  void aStartInTheBackgroundNamesAClientPortThatIsTaken() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      started(withDirectory(0));
+      started(withDirectory(1).clientPort(taken.getLocalPort()));
+      started(withDirectory(2));
+      String message = assertThrows(CompletionException.class, this::awaitStarts).getMessage();
+      assertTrue(message.contains("cannot listen on 127.0.0.1:" + taken.getLocalPort()), message);
+    }
+  }
+
+  @Test
   void aStartThatTimesOutNamesTheAddressesThatDoNotAnswer() {
     EmbeddedStateTest.assertTimeoutNames("127.0.0.1:" + ports[1], instance(0).name("app-0"));
   }
@@ -365,6 +391,7 @@ class JoinedMembersTest {
     assertEquals(Duration.ofSeconds(3), joined.electionTimeout());
     assertFalse(joined.get(HttpSettings.ENABLE_GRPC_GATEWAY));
     assertEquals("127.0.0.1", joined.listenPeerUrls().get(0).getHost());
+    assertNotEquals(0, joined.listenClientUrls().get(0).getPort());
     assertEquals(
         new AutoCompaction.Off(), configOf(started(EmbeddedBalsa.builder())).autoCompaction());
   }

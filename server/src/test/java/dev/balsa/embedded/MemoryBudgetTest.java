@@ -169,6 +169,7 @@ class MemoryBudgetTest {
                         .directory(directory.resolve("m" + port))
                         .join(join)
                         .port(port)
+                        .clientPort(Ports.free())
                         .startAsync())
             .toList();
     try {

@@ -40,6 +40,7 @@ class QuietLogTest {
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(",")))
         .port(ports[index])
+        .clientPort(Ports.free())
         .log(log);
   }
 

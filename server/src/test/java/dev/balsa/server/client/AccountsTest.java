@@ -57,6 +57,7 @@ class AccountsTest {
           EmbeddedBalsa.builder()
               .join(Arrays.stream(ports).mapToObj(it -> "127.0.0.1:" + it).toArray(String[]::new))
               .port(port)
+              .clientPort(Ports.free())
               .joinSecretValue("0123456789abcdef".repeat(4))
               .directory(directory.resolve("app-" + port))
               .startAsync());

@@ -189,6 +189,7 @@ class ReleasedDataTest extends OwnDirectory {
                 .directory(cluster.resolve("m" + i))
                 .join(join)
                 .flag("listen-peer-urls", Ports.url(ports[i]))
+                .clientPort(Ports.free())
                 .startAsync());
       }
       members.forEach(member -> member.ready().join());
