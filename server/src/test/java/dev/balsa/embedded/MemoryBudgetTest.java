@@ -13,6 +13,7 @@ import dev.balsa.api.PutRequest;
 import dev.balsa.client.Reply;
 import dev.balsa.programs.ChildJvm;
 import dev.balsa.programs.Eventually;
+import dev.balsa.programs.Ports;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -22,6 +23,7 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -152,7 +154,7 @@ class MemoryBudgetTest {
   @Tag("extended")
   void aSteadyMemberOfAClusterLeavesItsHostAllBut22Mebibytes(@TempDir Path directory)
       throws Exception {
-    List<Integer> ports = FreePorts.choose(3);
+    List<Integer> ports = Arrays.stream(Ports.free(3)).boxed().toList();
     String join = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     Process host =
         ChildJvm.quick("-Xmx256m", "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:-UseTLAB")
