@@ -39,7 +39,8 @@ record AdviceText(boolean spring, boolean kubernetes) {
   }
 
   private static String majority() {
-    return "A member with data is ready only when it reaches a majority of the voters";
+    return "A member of a cluster is ready only when it reaches a majority of the voters and has"
+        + " caught up with them";
   }
 
   private String service() {

@@ -18,12 +18,12 @@ import org.springframework.util.StringUtils;
  *     the member is a cluster of its own
  * @param directory where the member keeps its data, on a volume that outlasts the instance. With
  *     balsa.embedded.join, either this or balsa.embedded.temporary-directory is required
- * @param port the port at which the other members reach this one; by default the first free one
- *     that balsa.embedded.join lists for this host, or 2380
- * @param clientPort the port for etcd clients and for instances whose member is down; 0 for a free
- *     one, -1 for none. The default is 2379 if the other members reach this one at 2380, and
- *     otherwise a free port. With a join secret, clients need that secret
- * @param name the member's name; by default that of the host
+ * @param port with join, the port at which the other members reach this one; by default the first
+ *     free one that balsa.embedded.join lists for this host, or 2380
+ * @param clientPort with join, the port for etcd clients and for instances whose member is down; 0
+ *     for a free one, -1 for none. The default is 2379 if the other members reach this one at 2380,
+ *     and otherwise a free port. With a join secret, clients need that secret
+ * @param name the member's name; by default that of the host, or m1 without join
  * @param clusterName the name of the cluster; members of other clusters are ignored
  * @param voters how many members vote; by default 3. It can raise the number that the cluster has
  *     stored, unless you have run set-voters, but never lowers it
