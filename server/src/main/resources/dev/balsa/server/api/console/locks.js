@@ -8,7 +8,7 @@
  * of their own.
  */
 import { call } from './api.js';
-import { beginning, decode, prefixRange } from './bytes.js';
+import { beginning, decode, encode, prefixRange } from './bytes.js';
 import { button, count, fill, h, icon, keyText, refill, some, span, when } from './dom.js';
 import { keepFresh } from './fresh.js';
 import { readAll } from './jobs.js';
@@ -26,15 +26,32 @@ const LISTED = 20;
 const PREVIEW = 200;
 const REFRESH_MILLIS = 4000;
 
+/** @param {Bytes} key */
+const parentOf = key => key.slice(0, key.lastIndexOf('/') + 1);
+
 /**
  * The prefix of the queue that a key belongs to, by the rule of the Java client's QueueKeys; empty if there is none.
  *
  * @param {Bytes} key @param {string} lease
  */
 function queueOf(key, lease = '0') {
-  const prefix = key.slice(0, key.lastIndexOf('/') + 1);
+  const prefix = parentOf(key);
   const isNamed = [hex(lease), BigInt(lease).toString(16), lease].some(id => (key + '-').startsWith(prefix + id + '-'));
   return lease !== '0' && isNamed && ![JOB, GROUP, QUEUE].some(infix => key.includes(infix)) ? prefix : '';
+}
+
+/**
+ * The oldest keys with a prefix. Other keys may hide the queue, such as the orders beside the lock "orders". Then its keys
+ * are read one by one, if the leases have named them all.
+ *
+ * @param {Bytes} prefix @param {Bytes[]|null} queued the keys of all queues; null if some may be missing @param {{signal: AbortSignal}} options
+ */
+async function oldestKeys(prefix, queued, options) {
+  const read = (/** @type {object} */ query) => call('/v3/kv/range', { ...query, keys_only: true, serializable: true }, options);
+  const oldest = await read({ ...prefixRange(prefix), sort_target: 'CREATE', sort_order: 'ASCEND', limit: MOST });
+  if (!oldest.more || !queued) return oldest;
+  const kvs = await readAll(queued.filter(key => parentOf(key) === prefix), async key => (await read({ key: encode(key) })).kvs?.[0]);
+  return { kvs: kvs.sort((a, b) => Number(BigInt(a.create_revision) - BigInt(b.create_revision))) };
 }
 
 /** @type {import('./app.js').MakePage} */
@@ -49,8 +66,9 @@ export default function locks(_, leaving) {
     const options = { signal };
     const { leases: all = [] } = await call('/v3/lease/leases', {}, options);
     const leases = await readAll(all.slice(0, searched).map((/** @type {any} */ lease) => lease.ID), ID => inspect(ID, options));
-    const prefixes = new Set(leases.flatMap(lease => lease.keys.map((/** @type {Bytes} */ key) => queueOf(key, lease.ID))).filter(Boolean));
-    const cards = await readAll([...prefixes].sort(), prefix => card(prefix, options));
+    const queued = leases.flatMap(lease => lease.keys.filter((/** @type {Bytes} */ key) => queueOf(key, lease.ID)));
+    const isComplete = all.length <= searched && !leases.some(lease => lease.hidden);
+    const cards = await readAll([...new Set(queued.map(parentOf))].sort(), prefix => card(prefix, isComplete ? queued : null, options));
     fill(summary, some(cards.length, 'queue') + '.', all.length > searched && ` Searched ${count(searched)} of ${count(all.length)} leases for their names.`,
       !!cards.length && ' Clients are served in this order. The keys do not say how many at once: one for a mutex or an election, several for a semaphore or a read lock.');
     refill(list, cards, !cards.length && h('div', { class: 'nothing' }, icon('locks'), h('h3', null, 'No locks or elections'),
@@ -61,10 +79,9 @@ export default function locks(_, leaving) {
     }, { kind: 'more' }));
   }
 
-  /** @param {Bytes} prefix @param {{signal: AbortSignal}} options */
-  async function card(prefix, options) {
-    const query = { ...prefixRange(prefix), sort_target: 'CREATE', sort_order: 'ASCEND', limit: MOST, keys_only: true, serializable: true };
-    const oldest = await call('/v3/kv/range', query, options).catch(e => (e.isDenied ? { denied: true } : Promise.reject(e)));
+  /** @param {Bytes} prefix @param {Bytes[]|null} queued @param {{signal: AbortSignal}} options */
+  async function card(prefix, queued, options) {
+    const oldest = await oldestKeys(prefix, queued, options).catch(e => (e.isDenied ? { denied: true } : Promise.reject(e)));
     /** @type {any[]} */
     const queue = (oldest.kvs || []).filter((/** @type {any} */ kv) => queueOf(decode(kv.key), kv.lease) === prefix);
     const note = oldest.denied ? 'You may not read the whole queue.' : oldest.more && `Read the oldest ${count(MOST)} of ${count(oldest.count)} keys with this prefix.`;

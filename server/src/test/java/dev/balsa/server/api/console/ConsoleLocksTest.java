@@ -62,6 +62,20 @@ class ConsoleLocksTest extends ConsoleFixture {
   }
 
   @Test
+  void aQueueIsWholeBesideManyOlderKeysWithItsPrefix() throws Exception {
+    long early = grant();
+    String first = join("orders", grant(), "");
+    IntStream.range(0, 1_000)
+        .mapToObj(i -> balsa.client().kv().put("orders/" + i, ""))
+        .toList()
+        .forEach(Reply::await);
+    List<String> queue = List.of(first, join("orders", grant(), ""), join("orders", early, ""));
+    open("locks");
+    browser.see(".members", "orders");
+    assertEquals(queue, listedLeases());
+  }
+
+  @Test
   void aQueueIsWholeAlthoughItsFirstLeaseIsNotAmongThoseThatAreSearched() throws Exception {
     long last = balsa.client().leases().grantUnattended(Duration.ofDays(1)).await();
     List<String> queue = List.of(join("lock", last, ""), join("lock", grant(), ""));
