@@ -94,7 +94,8 @@ export default function changes(first, leaving) {
    */
   async function lookForNewer(signal) {
     const { revision } = await call('/balsa/moment', { at: 'now' }, { signal });
-    if (revision === checked || !newer.hidden) return;
+    if (BigInt(revision) < BigInt(checked)) await load(signal); // another store, or a member that lags
+    if (BigInt(revision) <= BigInt(checked) || !newer.hidden) return;
     const { changes: [latest] } = await call('/balsa/changes', { ...prefixRange(params.at || ''), limit: 1, preview: 1 }, { signal });
     newer.hidden = !latest || BigInt(latest.kv.mod_revision) <= BigInt(checked);
     checked = revision;

@@ -1,6 +1,6 @@
 // @ts-check
 /** Changes as they happen. */
-import { watch } from './api.js';
+import { call, watch } from './api.js';
 import { decode, fromText, prefixRange, toLooseText } from './bytes.js';
 import { fill, h, icon, refill, some } from './dom.js';
 import { prefixField, row } from './events.js';
@@ -19,8 +19,8 @@ export default function live(first, leaving) {
   let seen = 0;
   /** @type {{seen: number, entries: Entry[]}|null} what there was when the pause began */
   let paused = null;
-  /** Whether changes were compacted before they could be shown. */
-  let missed = false;
+  /** Why changes may be missing; empty if none are. */
+  let missed = '';
   /** Whether the server has confirmed the watch: no change is missed from then on. */
   let there = false;
   /** The revision at which the watch resumes; 0 for now. */
@@ -55,7 +55,7 @@ export default function live(first, leaving) {
     refill(pause, icon(paused ? 'play' : 'pause'), h('span', null, paused ? 'Resume' : 'Pause'));
     const changes = some(seen, 'change') + (seen > MOST ? `. The latest ${MOST}${filter.value && ' that match'} are listed.` : '.');
     fill(state, why ? 'Not watching.' : !there ? 'Connecting…' : paused ? 'Paused. ' + some(seen - paused.seen, 'new change') + '.' : seen ? changes : 'Waiting for changes…',
-      missed && ' Some changes were compacted before they could be shown.');
+      missed && ' ' + missed);
   }
 
   function draw() {
@@ -69,7 +69,8 @@ export default function live(first, leaving) {
     matches = [];
     seen = 0;
     from = 0n;
-    missed = there = false;
+    missed = '';
+    there = false;
     paused &&= { seen, entries: [] };
   }
 
@@ -98,6 +99,17 @@ export default function live(first, leaving) {
   }
 
   /**
+   * Whether the store has never reached the revisions that were shown, so that the watch would wait for them. A member
+   * that only lags answers this read after it has caught up.
+   *
+   * @param {AbortSignal} signal
+   */
+  async function isReplaced(signal) {
+    const { header } = await call('/v3/kv/range', { key: prefixRange(params.at || '').key, count_only: true }, { signal });
+    return BigInt(header.revision) + 1n < from;
+  }
+
+  /**
    * Watches the prefix, from where the last connection broke.
    *
    * @param {AbortSignal} signal @param {() => void} current
@@ -107,13 +119,19 @@ export default function live(first, leaving) {
     for await (const answer of watch({ ...prefixRange(params.at || ''), start_revision: from ? String(from) : undefined }, signal)) {
       if (answer.canceled) {
         from = 0n;
-        missed = true;
+        missed = 'Some changes were compacted before they could be shown.';
         break;
       }
       if (answer.created) {
+        connectedAt = BigInt(answer.header.revision);
+        if (connectedAt + 1n < from && await isReplaced(signal)) {
+          forget();
+          missed = 'The store has been replaced; History has its first changes.';
+          draw();
+          break;
+        }
         there = true;
         why = null;
-        connectedAt = BigInt(answer.header.revision);
         from ||= connectedAt + 1n;
         current();
         draw();

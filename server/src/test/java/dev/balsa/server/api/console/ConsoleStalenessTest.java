@@ -10,6 +10,7 @@ import dev.balsa.client.Reply;
 import dev.balsa.programs.Eventually;
 import dev.balsa.programs.cluster.Relay;
 import java.net.URI;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,11 @@ class ConsoleStalenessTest extends ConsoleFixture {
   private static final String STALE = "This page may be out of date";
 
   private Relay relay() {
-    return new Relay(URI.create(balsa.endpoints().get(0)).getPort());
+    return new Relay(port());
+  }
+
+  private int port() {
+    return URI.create(balsa.endpoints().get(0)).getPort();
   }
 
   private static String address(Relay relay, String page) {
@@ -145,6 +150,30 @@ class ConsoleStalenessTest extends ConsoleFixture {
     browser.click("#stale button", "Log in");
     logIn("ann");
     browser.miss(STALE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"live", "history"})
+  void changesGoOnAfterTheMemberHasStartedWithAnEmptyStore(String page) throws Exception {
+    AtomicInteger member = new AtomicInteger(port());
+    try (Relay relay = new Relay(member::get)) {
+      browser.open(address(relay, "live"));
+      browser.see("Waiting for changes");
+      for (int i = 1; i <= 3; i++) {
+        balsa.client().kv().put("earlier/" + i, "").await();
+      }
+      browser.open(address(relay, page));
+      browser.see(".change", "earlier/3");
+      start();
+      member.set(port());
+      browser.see(
+          page.equals("live")
+              ? "Waiting for changes… The store has been replaced"
+              : "No changes yet");
+      balsa.client().kv().put("later", "").await();
+      browser.see(page.equals("live") ? "later" : "There are newer changes");
+      browser.miss("earlier/3");
+    }
   }
 
   @Test
