@@ -328,6 +328,30 @@ class ConsoleCommandTest {
   @Test
   @Tag("extended")
   @Needs({Program.CHROMEDRIVER, Program.CHROMIUM})
+  void unsavedTextDoesNotKeepATabFromFollowingAnotherLink() throws Exception {
+    balsa = EmbeddedBalsa.builder().listen().start();
+    balsa.client().kv().put("a", "classified").await();
+    open();
+    try (Browser browser = Browser.start()) {
+      browser.open(link + "#/keys?key=a");
+      browser.click("button", "Edit");
+      browser.see("textarea", "");
+      // WebDriver always answers "Leave", so the page records whether a user could have stayed.
+      browser.run(
+          """
+          document.querySelector('textarea').value += ' and unsaved';
+          addEventListener('beforeunload', event => { sessionStorage.asked = event.defaultPrevented; });
+          open(arguments[0])""",
+          link.toString().replace(token(), "another"));
+      Eventually.equal(
+          "false", () -> browser.run("return String(sessionStorage.asked)").getAsString());
+      browser.see("main", "The console is not available");
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  @Needs({Program.CHROMEDRIVER, Program.CHROMIUM})
   void anOldLinkAndAnOldPasswordAreNamedAsTheCause() throws Exception {
     balsa = securedMember().flag("root-password", "pw").start();
     open("--secret", SECRET, "--user", "root:pw");

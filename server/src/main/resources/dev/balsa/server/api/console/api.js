@@ -19,9 +19,6 @@ if (linkToken) {
   history.replaceState(null, '', location.pathname + location.hash);
 }
 
-// Another tab has logged out, or has opened a new link, which may be another user's.
-addEventListener('storage', event => event.key === LINK && location.reload());
-
 const currentToken = () => (throughBalsactl ? localStorage.getItem(LINK) : sessionStorage.getItem(TOKEN));
 
 /** The gRPC codes of requests that were not applied. */
@@ -90,6 +87,13 @@ export function loginWith(ask) {
 
 // In this tab only, and never in an address: a link does not pass on its sender's rights.
 export const user = () => sessionStorage.getItem(USER) || '';
+
+/** A new link may be another user's. */
+const identity = () => (throughBalsactl ? currentToken() : user());
+const firstIdentity = identity();
+
+/** Whether the page was loaded for someone else. */
+export const hasUserChanged = () => identity() !== firstIdentity;
 
 /** @param {string} name @param {string} password */
 export async function login(name, password) {

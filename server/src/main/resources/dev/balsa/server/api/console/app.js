@@ -1,7 +1,7 @@
 // @ts-check
 /** The frame around the pages: navigation, the user, the state of this member. */
 import access from './access.js';
-import { call, loginWith, login, logout, promptly, throughBalsactl, user } from './api.js';
+import { call, hasUserChanged, loginWith, login, logout, promptly, throughBalsactl, user } from './api.js';
 import changes from './changes.js';
 import cluster from './cluster.js';
 import { ask, button, complain, discard, field, fill, h, icon, notify, renewTimes } from './dom.js';
@@ -135,25 +135,39 @@ async function keepLooking() {
 
 document.addEventListener('visibilitychange', () => document.hidden || look());
 
-async function logOut() {
-  if (losesEdits({ page: '', params: {} }) && !await discard()) return;
+/**
+ * Nothing of the last user may stay: no value, no typed text, and no request that waits for the login. A reload has to
+ * follow. It is not enough, because it waits for the member and can be stopped.
+ */
+function clearPage() {
   discardEdits();
   leaving.abort();
+  fill(document.body);
+  document.body.hidden = true; // a late answer may still open a dialog
+}
+
+/** Another user gets a new page. */
+function followUser() {
+  if (!hasUserChanged()) return;
+  clearPage();
+  location.reload();
+}
+
+addEventListener('storage', followUser); // another tab has logged out, or has opened a new link
+addEventListener('pageshow', followUser); // the browser has kept this page for its Back button
+
+async function logOut() {
+  if (losesEdits({ page: '', params: {} }) && !await discard()) return;
+  clearPage();
   sessionStorage.setItem(FAREWELL, await logout());
   location.reload();
 }
 
-/**
- * Another user gets a new page. Nothing of the last one may stay: no value, no typed text, and no request that waits for the login.
- *
- * @param {FormData} form
- */
+/** @param {FormData} form */
 async function logIn(form) {
-  const last = user();
   await login(String(form.get('name')), String(form.get('password')));
-  if (user() === last) return lookAround();
-  discardEdits();
-  location.reload();
+  if (!hasUserChanged()) return lookAround();
+  followUser();
   return new Promise(() => {});
 }
 

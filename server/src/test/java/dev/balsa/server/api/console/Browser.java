@@ -52,7 +52,8 @@ public final class Browser implements AutoCloseable {
   private final Path profile;
   private final String session;
 
-  private Browser(Process driver, String address, Path profile, String program) throws IOException {
+  private Browser(Process driver, String address, Path profile, String program, boolean cachesPages)
+      throws IOException {
     this.driver = driver;
     this.profile = profile;
     List<String> flags =
@@ -69,7 +70,8 @@ public final class Browser implements AutoCloseable {
                 // Saves processes: for the browser's own controls, for a spare page and for each
                 // visited one.
                 "--disable-features=InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
-                    + "PreloadTopChromeWebUI,SpareRendererForSitePerProcess,BackForwardCache",
+                    + "PreloadTopChromeWebUI,SpareRendererForSitePerProcess"
+                    + (cachesPages ? "" : ",BackForwardCache"),
                 "--disable-dev-shm-usage",
                 "--window-size=1280,800",
                 // Host names in .example resolve to this machine, and all others to nothing.
@@ -91,6 +93,15 @@ public final class Browser implements AutoCloseable {
 
   /** Starts a browser. */
   public static Browser start() throws IOException {
+    return start(false);
+  }
+
+  /** Starts a browser that keeps visited pages alive for its Back button, as those of users do. */
+  static Browser startWithBackForwardCache() throws IOException {
+    return start(true);
+  }
+
+  private static Browser start(boolean cachesPages) throws IOException {
     Path program = Program.CHROMIUM.path();
     Path driver = Program.CHROMEDRIVER.path();
     for (int attempt = 1; ; attempt++) {
@@ -99,7 +110,7 @@ public final class Browser implements AutoCloseable {
       try {
         String address = "http://127.0.0.1:" + port(process);
         Path profile = Files.createTempDirectory("balsa-browser");
-        return new Browser(process, address, profile, program.toString());
+        return new Browser(process, address, profile, program.toString(), cachesPages);
       } catch (IOException | RuntimeException e) {
         process.destroy();
         // The driver chooses a port that is free for IPv6, and ends if IPv4 uses it already.
@@ -149,6 +160,11 @@ public final class Browser implements AutoCloseable {
   /** Opens a URL. */
   public void open(String address) throws IOException {
     send("POST", session + "/url", Map.of("url", address));
+  }
+
+  /** Presses the Back button. */
+  void back() throws IOException {
+    send("POST", session + "/back", Map.of());
   }
 
   /** Runs the body of a function in the page. */

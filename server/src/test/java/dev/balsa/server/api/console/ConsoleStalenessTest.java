@@ -1,6 +1,7 @@
 package dev.balsa.server.api.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.balsa.client.Auth;
@@ -150,6 +151,25 @@ class ConsoleStalenessTest extends ConsoleFixture {
     browser.click("#stale button", "Log in");
     logIn("ann");
     browser.miss(STALE);
+  }
+
+  @Test
+  void aLogOutClearsThePageWithoutWaitingForTheMember() throws Exception {
+    balsa.client().kv().put("a", "classified").await();
+    letAnn(Auth.Access.READ, KeyRange.all());
+    try (Relay relay = relay()) {
+      browser.open(address(relay, "keys?key=a"));
+      logIn("ann");
+      browser.see("main", "classified");
+      relay.hold();
+      // One script, because WebDriver would wait for the reload, and so for the member.
+      String logOut =
+          "document.querySelector('#person button').click(); return document.body.textContent";
+      String page = browser.run(logOut).getAsString();
+      relay.restore();
+      assertFalse(page.contains("classified"), page);
+      browser.see("dialog", "This tab has forgotten your token");
+    }
   }
 
   @ParameterizedTest
