@@ -84,7 +84,15 @@ class EmbeddedQueueTest {
               }
             });
       }
-      assertThrows(RetryLaterException.class, () -> queue.add("one more").await());
+      // Recent writes are overestimated, so a few may still fit. The reserve would take thousands.
+      WorkQueue<String> other = WorkQueue.of(client, "other", String.class);
+      assertThrows(
+          RetryLaterException.class,
+          () -> {
+            for (int i = 0; i < 200; i++) {
+              other.add("one more").await();
+            }
+          });
       Duration brief = Duration.ofMillis(1);
       try (Worker _ =
           queue
