@@ -50,8 +50,8 @@ public final class ValueCodec<V> {
   private final @Nullable JsonCodec<V> json;
 
   /**
-   * The last result of an update that had nothing to keep. Waiting updates of a record pass it on
-   * to each other, and so need not examine it.
+   * What the last update of any key has encoded, if that cannot have unknown fields. A record with
+   * these bytes needs no merge, which helps consecutive updates of one record.
    */
   private volatile @Nullable Bytes lastPlain;
 
@@ -169,11 +169,9 @@ public final class ValueCodec<V> {
     if (json == null) {
       return encoded;
     }
-    if (stored != null) {
-      return mergeJson(key, stored, encoded);
-    }
-    lastPlain = encoded;
-    return encoded;
+    boolean keepsNothing = stored == null || stored.equals(lastPlain);
+    lastPlain = json.readsAllItWrites() ? encoded : null;
+    return keepsNothing ? encoded : mergeJson(key, stored, encoded);
   }
 
   /** Whether an update may keep something of the stored bytes. */

@@ -110,6 +110,11 @@ public final class JsonCodec<V> {
     return respelled.isEmpty() ? value : readChecked(stored.with(respelled), passes - 1);
   }
 
+  /** False for a mapper of the application, which may write a property that it never reads. */
+  public boolean readsAllItWrites() {
+    return schema != null;
+  }
+
   /** Whether the text is all that the class writes for its value, so that it needs no merge. */
   public boolean isPlain(String text, V value) throws Exception {
     return text.equals(writer.convert(value));
