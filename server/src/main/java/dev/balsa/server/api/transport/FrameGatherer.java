@@ -94,15 +94,25 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
     if (gathered == null) {
       return;
     }
-    ByteBuf whole = fitted(ctx, gathered);
-    gathered = null;
     if (waiting.isEmpty()) {
-      ctx.write(whole, ctx.voidPromise());
+      ctx.write(take(ctx), ctx.voidPromise());
       return;
     }
+    // Allocates first, so that a full heap loses no frame. Otherwise the client could not read the
+    // GOAWAY that follows and names the cause.
     List<ChannelPromise> promises = waiting;
-    waiting = new ArrayList<>(promises.size());
-    ctx.write(whole).addListener(written -> complete(promises, written.cause()));
+    List<ChannelPromise> next = new ArrayList<>(promises.size());
+    ChannelPromise all =
+        ctx.newPromise().addListener(written -> complete(promises, written.cause()));
+    ByteBuf whole = take(ctx);
+    waiting = next;
+    ctx.write(whole, all);
+  }
+
+  private ByteBuf take(ChannelHandlerContext ctx) {
+    ByteBuf whole = fitted(ctx, gathered);
+    gathered = null;
+    return whole;
   }
 
   /**
