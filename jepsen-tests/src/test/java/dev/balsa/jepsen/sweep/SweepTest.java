@@ -127,10 +127,11 @@ class SweepTest {
         Scenario.RESTART_AFTER_CRASH,
         Variant.STANDALONE_ENCRYPTED,
         "OOM-lasting new DataEncryption\\.");
-    check(
-        Scenario.RESTART_AFTER_CRASH,
-        Variant.EMBEDDED,
-        "OOM-lasting new MemberIds.*DirectoryCheck.afterStart");
+    // The list lacks this case, because the thread has passed the same allocation before.
+    String afterStart =
+        "restart-after-crash embedded OOM-lasting new MemberIds.clusterId balsa-start-m"
+            + " EmbeddedLifecycle.startOnRequest>Lifecycle.start>DirectoryCheck.afterStart";
+    assertEquals(1, passes(sweep, List.of(SweepCase.parse(afterStart).orElseThrow())));
     check(Scenario.RECEIVE_SNAPSHOT, Variant.STANDALONE, "OOM-lasting new PeerEventLoops.start");
   }
 
@@ -264,6 +265,12 @@ class SweepTest {
   @Tag("extended")
   void aSocketWhoseHandlersRunOutOfMemoryIsClosed() throws Exception {
     check(Scenario.REBUILD, Variant.STANDALONE, "OOM-lasting .*ConnectGate.observer");
+  }
+
+  @Test
+  @Tag("extended")
+  void aClientLearnsThatItsConnectionHasRunOutOfMemory() throws Exception {
+    check(Scenario.READS, Variant.EMBEDDED, "OOM-once new FrameGatherer.passOn");
   }
 
   @Test
