@@ -269,8 +269,9 @@ class SweepTest {
 
   @Test
   @Tag("extended")
-  void aClientLearnsThatItsConnectionHasRunOutOfMemory() throws Exception {
-    check(Scenario.READS, Variant.EMBEDDED, "OOM-once new FrameGatherer.passOn");
+  void aConnectionWhoseFirstFlushRunsOutOfMemoryNamesTheCause() throws Exception {
+    check(
+        Scenario.READS, Variant.EMBEDDED, "OOM-once new FrameGatherer.passOn .*PortSniffer.decode");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,12 +54,20 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     if (!(message instanceof ByteBuf chunk) || chunk.readableBytes() > MAX_CHUNK_BYTES) {
-      passOn(ctx);
+      try {
+        passOn(ctx);
+      } catch (OutOfMemoryError e) {
+        ReferenceCountUtil.release(message); // Netty only fails the promise
+        throw e;
+      }
       ctx.write(message, promise);
       return;
     }
-    room(chunk.readableBytes()).writeBytes(chunk);
-    chunk.release();
+    try {
+      room(chunk.readableBytes()).writeBytes(chunk);
+    } finally {
+      chunk.release();
+    }
     if (!promise.isVoid()) {
       waiting.add(promise);
     }
@@ -86,8 +95,11 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-    passOn(ctx);
-    ctx.close(promise);
+    try {
+      passOn(ctx);
+    } finally {
+      ctx.close(promise);
+    }
   }
 
   private void passOn(ChannelHandlerContext ctx) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.netty.shaded.io.netty.buffer.AbstractByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -109,6 +110,53 @@ class FrameGathererTest {
     assertEquals(piece(100, 2), left);
     assertEquals(100, left.capacity());
     assertTrue(late.isSuccess());
+  }
+
+  private static final class FullHeap extends AbstractByteBufAllocator {
+    @Override
+    protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+      throw new OutOfMemoryError("Java heap space");
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+      return newHeapBuffer(initialCapacity, maxCapacity);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+      return false;
+    }
+  }
+
+  /** Afterwards, passing the gathered buffer on needs a copy, which fails. */
+  private void gatherForASlowClientAndFillTheHeap() {
+    channel.write(piece(9, 1));
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    channel.config().setAllocator(new FullHeap());
+  }
+
+  @Test
+  void releasesASmallBufferThatItCannotGather() {
+    channel.config().setAllocator(new FullHeap());
+    ByteBuf small = piece(9, 1);
+    assertTrue(channel.write(small).cause() instanceof OutOfMemoryError);
+    assertEquals(0, small.refCnt());
+  }
+
+  @Test
+  void releasesALargeBufferThatItCannotPassOn() {
+    gatherForASlowClientAndFillTheHeap();
+    ByteBuf large = piece(FrameGatherer.MAX_CHUNK_BYTES + 1, 1);
+    assertTrue(channel.write(large).cause() instanceof OutOfMemoryError);
+    assertEquals(0, large.refCnt());
+  }
+
+  @Test
+  void closesAConnectionAlthoughTheHeapIsFull() {
+    gatherForASlowClientAndFillTheHeap();
+    channel.pipeline().close();
+    assertFalse(channel.isOpen());
   }
 
   @Test
