@@ -53,23 +53,18 @@ final class FrameGatherer extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-    if (!(message instanceof ByteBuf chunk) || chunk.readableBytes() > MAX_CHUNK_BYTES) {
-      try {
-        passOn(ctx);
-      } catch (OutOfMemoryError e) {
-        ReferenceCountUtil.release(message); // Netty only fails the promise
-        throw e;
-      }
-      ctx.write(message, promise);
-      return;
-    }
     try {
-      room(chunk.readableBytes()).writeBytes(chunk);
+      if (message instanceof ByteBuf chunk && chunk.readableBytes() <= MAX_CHUNK_BYTES) {
+        room(chunk.readableBytes()).writeBytes(chunk);
+        if (!promise.isVoid()) {
+          waiting.add(promise);
+        }
+      } else {
+        passOn(ctx);
+        ctx.write(ReferenceCountUtil.retain(message), promise);
+      }
     } finally {
-      chunk.release();
-    }
-    if (!promise.isVoid()) {
-      waiting.add(promise);
+      ReferenceCountUtil.release(message); // after an error, Netty only fails the promise
     }
   }
 
